@@ -59,7 +59,7 @@ func (w *Writer) Report(st incident.State) *playbooks.Report {
 		return nil
 	}
 
-	verdict := w.ReadCard(st)
+	verdict := wording.ReadCard(w.View(st))
 
 	d := *st.Diagnosis()
 	d.Findings = slices.Clone(d.Findings)

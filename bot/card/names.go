@@ -13,17 +13,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// ReadCard returns what an incident's card says. The incident must not be a list.
-func (w *Writer) ReadCard(state incident.State) wording.Verdict {
-	return wording.ReadCard(w.View(state))
-}
+// ReadTitle is [ReadTitle] for the present.
+func (w *Writer) ReadTitle(state incident.State) wording.Title { return ReadTitle(state, w.Now()) }
 
 // ReadUrgency returns the urgency that an incident's card shows.
 func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
 	if state.IsList() {
 		return wording.ReadUrgency(w.renderGatheringCard(state))
 	}
-	return w.ReadCard(state).Urgency
+	return w.ReadTitle(state).Urgency
 }
 
 // DescribeIncident is the card's title, and what it is about.

@@ -23,6 +23,25 @@ func (w *Writer) View(state incident.State) wording.View {
 
 // View is what a card shows of an incident at a moment.
 func View(state incident.State, words *playbooks.Set, now time.Time) wording.View {
+	view := viewWithoutSteps(state, now)
+	if state.IsList() { // it tells of no single case
+		view.Latest, view.History = nil, wording.History{Closure: view.History.Closure}
+		return view
+	}
+
+	view = FillSteps(view, state, words)
+	view.LastAnswer = describeLastAnswer(state, view.Situation)
+
+	return view
+}
+
+// ReadTitle returns the title of an incident's card, which must not be a list. It leaves out the steps, which take most
+// of a card's time.
+func ReadTitle(state incident.State, now time.Time) wording.Title {
+	return wording.ReadTitle(viewWithoutSteps(state, now))
+}
+
+func viewWithoutSteps(state incident.State, now time.Time) wording.View {
 	lead := state.Lead()
 	firing, resolved := state.Counts()
 	began, ended := state.Span()
@@ -84,14 +103,6 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 			view.StepsDone = append(view.StepsDone, describeSkippedStep(skipped))
 		}
 	}
-
-	if state.IsList() { // it tells of no single case
-		view.Latest, view.History = nil, wording.History{Closure: view.History.Closure}
-		return view
-	}
-
-	view = FillSteps(view, state, words)
-	view.LastAnswer = describeLastAnswer(state, view.Situation)
 
 	return view
 }

@@ -55,7 +55,7 @@ func (s Summary) Lasted() time.Duration { return time.Duration(s.Seconds) * time
 
 // TakeCard gives the summary the urgency of an incident's card, and its headline while the incident is open. Afterwards
 // the cause tells more than a card's "has recovered".
-func (s *Summary) TakeCard(state incident.State, card wording.Verdict) {
+func (s *Summary) TakeCard(state incident.State, card wording.Title) {
 	s.Urgency = card.Urgency
 	if state.IsOpen() {
 		s.Headline = card.Headline
@@ -90,8 +90,8 @@ type Query struct {
 	Subject incident.Subject
 	// Most bounds the list, 0 = all.
 	Most int
-	// ReadCard has each summary say what its card says. It is nil for a list of causes alone.
-	ReadCard func(incident.State) wording.Verdict
+	// ReadTitle has each summary say what its card says. It is nil for a list of causes alone.
+	ReadTitle func(incident.State) wording.Title
 }
 
 // errEnough ends a list that is long enough.
@@ -149,8 +149,8 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 			return nil, err
 		}
 
-		if q.ReadCard != nil {
-			sum.TakeCard(st, q.ReadCard(st))
+		if q.ReadTitle != nil {
+			sum.TakeCard(st, q.ReadTitle(st))
 		}
 		out = append(out, sum)
 	}

@@ -18,7 +18,7 @@ func (a *api) listIncidents(w http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 
-	query.ReadCard = a.server.Chat.Cards.ReadCard
+	query.ReadTitle = a.server.Chat.Cards.ReadTitle
 	incidents, err := history.List(r.Context(), a.server.Store, query, a.server.Now())
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func (a *api) showIncident(_ http.ResponseWriter, r *http.Request) (any, error) 
 
 	cards := a.server.Chat.Cards
 	if !record.Incident.IsList() {
-		record.TakeCard(record.Incident, cards.ReadCard(record.Incident))
+		record.TakeCard(record.Incident, cards.ReadTitle(record.Incident))
 	}
 
 	return apiIncident{Told: record.Told(), Diagnosis: cards.Report(record.Incident)}, nil

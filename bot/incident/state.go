@@ -134,11 +134,15 @@ func (s State) Find(key Key) *Case { return s.find(func(c *Case) bool { return c
 
 // Lead returns the case that the card shows, which is its worst, and the oldest among equals. It is never nil.
 func (s State) Lead() *Case {
-	lead := &Case{}
+	var lead *Case
 	for c := range s.each() {
-		if lead.Subject.Kind == "" || compareCases(c, lead) > 0 {
+		if lead == nil || lead.Subject.Kind == "" || compareCases(c, lead) > 0 {
 			lead = c
 		}
+	}
+
+	if lead == nil {
+		return &Case{}
 	}
 	return lead
 }

@@ -66,14 +66,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 				return usage("-o %s: wants text or json", output)
 			}
 
-			_, words, err := a.judging(f.config)
-			if err != nil {
-				return err
-			}
-
-			q := history.Query{ReadCard: func(state incident.State) wording.Verdict {
-				return wording.ReadCard(card.View(state, words, a.now()))
-			}}
+			q := history.Query{ReadTitle: func(state incident.State) wording.Title { return card.ReadTitle(state, a.now()) }}
 			if since != "" {
 				span, err := diagnose.ParseSpan(since)
 				if err != nil {

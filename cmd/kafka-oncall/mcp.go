@@ -218,7 +218,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 		return nil, errNoErrorFilter
 	}
 
-	ask := history.Query{Cluster: q.Cluster, Most: pastMost + 1, ReadCard: s.readCard}
+	ask := history.Query{Cluster: q.Cluster, Most: pastMost + 1, ReadTitle: s.readTitle}
 	switch {
 	case q.Group != "":
 		ask.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: q.Group}

@@ -50,13 +50,13 @@ func (s *assistant) viewCard(state incident.State) wording.View {
 	return card.View(state, s.playbooks(), s.a.now())
 }
 
-// readCard is what an assistant is told of an incident's card.
-func (s *assistant) readCard(state incident.State) wording.Verdict {
-	verdict := wording.ReadCard(s.viewCard(state))
+// readTitle is what an assistant is told of an incident's card.
+func (s *assistant) readTitle(state incident.State) wording.Title {
+	title := card.ReadTitle(state, s.a.now())
 	if hasNameToQuote(state) {
-		return wording.Verdict{Urgency: verdict.Urgency, Headline: nameIncident(state)}
+		title.Headline = nameIncident(state)
 	}
-	return verdict
+	return title
 }
 
 // listOpen returns a target's open incidents. Of a card with a name to quote it keeps only the urgency.

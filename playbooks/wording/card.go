@@ -79,6 +79,19 @@ func BuildCard(view View) richtext.Message {
 	return card
 }
 
+// buildTitleAlone returns the symbol and the headline that [Card] has, in a fraction of its time.
+func buildTitleAlone(view View) richtext.Rich {
+	if !view.hasFindings() {
+		return Card(view).Title
+	}
+
+	finding := primary(view)
+	card := richtext.Message{Title: buildTitle(view, finding, chooseHeadline(view, finding))}
+	tellHistory(&card, view, finding)
+
+	return richtext.WithTimes(card, view.now()).Title
+}
+
 func buildLookingCard(view View) richtext.Message {
 	what := "this question"
 	if len(view.Alerts) > 0 {

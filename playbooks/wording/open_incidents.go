@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -39,15 +38,10 @@ func NewOpenIncident(v View) OpenIncident {
 	finding := primary(v)
 	card := openCard{Message: Card(v), subject: finding.Subject, class: finding.Class}
 
-	headline, shown := splitTitle(card.Title)
-	urgency := shown.urgency()
+	title := ReadTitle(v)
+	_, shown := splitTitle(card.Title)
 
-	if v.isPlanned() { // a plan changes how the card looks, and not what was measured
-		v.PlannedUntil = time.Time{}
-		urgency = ReadUrgency(Card(v))
-	}
-
-	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: shown, card: &card}
+	return OpenIncident{ID: v.IncidentID, Headline: title.Headline, Urgency: title.Urgency, mark: shown, card: &card}
 }
 
 // findMark returns the mark on the incident's card, or that of its urgency if it wasn't read off a card.

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -16,6 +17,24 @@ type Verdict struct {
 	Next string `json:"next,omitempty"`
 	// Step is the playbook's step that Next tells. It is nil where Next says something else, such as to wait.
 	Step *richtext.Step `json:"-"`
+}
+
+// Title is the headline and the colour of a card.
+type Title struct {
+	Urgency  diagnose.Urgency
+	Headline string
+}
+
+// ReadTitle returns the title of an incident's card. The view needs no steps for that.
+func ReadTitle(view View) Title {
+	headline, shown := splitTitle(buildTitleAlone(view))
+
+	if view.isPlanned() { // a plan changes how the card looks, and not what was measured
+		view.PlannedUntil = time.Time{}
+		_, shown = splitTitle(buildTitleAlone(view))
+	}
+
+	return Title{Urgency: shown.urgency(), Headline: headline.String()}
 }
 
 // ReadCard returns what an incident's card says.
