@@ -156,12 +156,12 @@ func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
 		return present
 	}
 
-	present.Deadline = lead.Episode.Deadline
+	present.Deadline, present.CatchUpBy = lead.Episode.Deadline, lead.CatchUpBy()
 	if stop.Holds() {
 		present.Halted, present.Moving, present.ReadsOthers = stop.Since, stop.Moves > 0, stop.IsPartial
 	}
 	if isKept(lead) {
-		present.Sign, present.CatchUpBy = findPresentSign(lead), lead.CatchUpBy()
+		present.Sign = findPresentSign(lead)
 	}
 
 	return present

@@ -67,6 +67,24 @@ func TestCardTellsItsHistory(t *testing.T) {
 	}
 }
 
+func TestAnEvictionKeepsItsUrgencyWhileItsGroupMayCatchUp(t *testing.T) {
+	now := time.Date(2031, 3, 1, 2, 0, 0, 0, time.UTC)
+	present := Reading{CatchUpBy: now.Add(4 * time.Minute), Deadline: now.Add(time.Hour)}
+
+	for family, want := range map[diagnose.Family]string{
+		diagnose.FamilyEvictionTrigger: "Fix in working hours",
+		diagnose.FamilyStall:           "Wait until 02:04 UTC: it may catch up",
+	} {
+		finding := diagnose.Finding{Class: diagnose.PollInterval, Family: family, Subject: "group a", Headline: "Group a", Urgency: diagnose.Today}
+		diagnosis := diagnose.Diagnosis{At: now, Findings: []diagnose.Finding{finding}}
+
+		card := Card(View{Phase: PhaseFiring, Diagnosis: &diagnosis, History: History{Stage: StageUnhealthy, Present: present}})
+		if title := card.Title.String(); !strings.HasSuffix(title, want) {
+			t.Errorf("%s: %q, want %q", family, title, want)
+		}
+	}
+}
+
 func TestOpenIncidentKeepsAHeadlineWithATime(t *testing.T) {
 	since := time.Date(2031, 3, 1, 2, 0, 0, 0, time.UTC)
 	d := diagnose.Diagnosis{At: since, Findings: []diagnose.Finding{{Class: diagnose.SlowBatch, Subject: "group a", Headline: "Group a hangs", Urgency: diagnose.ActNow}}}

@@ -95,13 +95,16 @@ func onlyCatchesUp(view View, finding diagnose.Finding) bool {
 func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgency) string {
 	usual := marks[urgency].words
 	isUnknown := usual == ""
+	mayCatchUp := urgency == diagnose.Today && !view.History.Present.CatchUpBy.IsZero()
 
 	switch {
 	case isUnknown && finding.Class != "":
 		return describeUnknownUrgency(view, finding)
 	case isUnknown && view.Trouble != "" && len(view.Alerts) > 0:
 		return urgencyUnknown
-	case urgency == diagnose.Today && !view.History.Present.CatchUpBy.IsZero():
+	case mayCatchUp && eviction.IsTold(finding): // its step is due in any case, and the rates give no forecast yet
+		return usual
+	case mayCatchUp:
 		return "Wait until " + say.Clock(view.History.Present.CatchUpBy) + ": it may catch up"
 	case urgency == diagnose.Today:
 		return cmp.Or(explainDeadline(view, finding), usual)
