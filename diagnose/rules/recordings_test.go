@@ -165,3 +165,14 @@ func TestAnAbandonedJoinIsNoEvictionInSnapshots(t *testing.T) {
 		t.Errorf("%d evictions, want 2", got)
 	}
 }
+
+// A Spring consumer is cut off from the brokers for the second time, and its commit blocks for a minute.
+func TestACommitThatTheNetworkBlocksIsNoPollTimeout(t *testing.T) {
+	diagnosis := classifyRecording(t, "cut-off-in-commit", func(*diagnose.Evidence) {})
+
+	for _, finding := range diagnosis.Findings {
+		if finding.Class != diagnose.ClientUnreachable {
+			t.Errorf("%s: %s", finding.Class, finding.Headline)
+		}
+	}
+}

@@ -20,7 +20,7 @@ var rivals = []rival{
 	{diagnose.PollInterval, "how long it hadn't polled isn't visible", excludePollTimeout},
 	{diagnose.SessionTimeout, "nothing shows that its heartbeats went on", func(f *Features) string {
 		return cmp.Or(excludeExpiry(f), when(f.ended(), "its process ended"),
-			when(f.Process.Did == KeptPolling || f.said(RanOn), "its own metrics or log show that it went on running"))
+			when(f.Process.Did == CutOff || f.said(RanOn), "its own metrics or log show that it went on running"))
 	}},
 	{diagnose.RebalanceTimeout, "a rebalance may have waited for it", func(f *Features) string {
 		// A cooperative member commits all through a rebalance, which may have begun as the last one ended.
@@ -61,7 +61,7 @@ var rivals = []rival{
 		return when(!f.AwaitedLeader, "nothing points to a rebalance that waited for its leader")
 	}},
 	{diagnose.CoordinatorTrouble, "nothing shows whether its coordinator was well", func(f *Features) string {
-		hasOwnTrouble := f.Coordinator.Trouble == "" && (f.ended() || f.said(WokeLate) || (f.Process.Did != "" && f.Process.Did != KeptPolling))
+		hasOwnTrouble := f.Coordinator.Trouble == "" && (f.ended() || f.said(WokeLate) || (f.Process.Did != "" && f.Process.Did != CutOff))
 		return cmp.Or(excludeExpiry(f), when((f.Coordinator.Served && !f.droppedAllBriefly()) || hasOwnTrouble, "its coordinator went on serving others"))
 	}},
 	{diagnose.RemovedByAdmin, "a member that somebody removes goes without a pause too", func(f *Features) string {
@@ -112,7 +112,7 @@ func excludePollTimeout(f *Features) string {
 		when(!f.mayHavePolledLate() && f.said(Expired), "the broker's log says that its session ran out"),
 		when(f.wentBeforePollLimit(), "it had committed, or had joined, within max.poll.interval.ms"),
 		when(wentAtSession, "it was out just one session timeout after its last commit"),
-		when(polledInTime || f.Process.Did == KeptPolling, "its own metrics show that it polled in time"),
+		when(polledInTime || f.Process.Did == CutOff, "its own metrics show that it polled in time"),
 		when(f.Pod.Ended == yes && !f.lived(), "its pod ended"))
 }
 

@@ -23,7 +23,7 @@ const (
 	Collected    Deed = "collected garbage"
 	Froze        Deed = "froze"
 	StoppedPolls Deed = "stopped polling"
-	KeptPolling  Deed = "kept polling"
+	CutOff       Deed = "ran on without heartbeats"
 )
 
 const (
@@ -151,22 +151,26 @@ func (g *Group) readClient(client *diagnose.Client, f *Features, isOnlyOne bool)
 	explainsStaleHeartbeat := p.LongestPoll >= late || wasJoining || mayBeSuccessors
 	hasOutlivedDrop := f.IsBack() && (f.lived() || (f.SentLeave == no && f.UsedOldID != no))
 	fillsGap := gapAtDrop > 0 && p.LongestPoll >= max(late, gapAtDrop-2*interval) && p.LongestPoll <= gapAtDrop+interval
+	hasStoppedPolling := beatWithoutPolling(ages, f, p.LongestPoll, late) || (wasScraped && gapAtDrop == 0 && wasInPollAtDrop(client, f, late, interval))
 	outlastsSession := f.Session.Known && f.AtSession != TooLong && max(p.LongestPoll, gapAtDrop) >= f.Session.Duration-min(heartbeat, f.Session.Duration/3)
 
 	switch stale := findStaleHeartbeat(ages, f, late); {
 	case p.GC >= max(late, max(p.LongestPoll, f.Stall.Min)*2/3):
 		p.Did = Collected
-	case beatWithoutPolling(ages, f, p.LongestPoll, late), wasScraped && gapAtDrop == 0 && wasInPollAtDrop(client, f, late, interval):
+	case hasStoppedPolling && gapAtDrop == 0 && lostHeartbeatsBeforeDrop(ages, f):
+		p.Did = CutOff
+		p.citations = []diagnose.Citation{CiteClient(client, diagnose.SignalLastHeartbeat, "its heartbeats ended before it was out, while its process ran on")}
+	case hasStoppedPolling:
 		p.Did = StoppedPolls
 	case hasStartedAnew(client, f.Out): // the gap in its scrapes is no pause of one process
 	case fillsGap, outlastsSession:
 		p.Did = Froze
 	case explainsStaleHeartbeat:
 	case stale > 0:
-		p.Did = KeptPolling
+		p.Did = CutOff
 		p.citations = []diagnose.Citation{CiteClient(client, diagnose.SignalLastHeartbeat, "last heartbeat "+say.Seconds(stale)+" ago, while it went on polling")}
 	case isOnlyOne && p.CoversDrop && p.LongestStall < late && f.Session.Known && f.AtSession == Due && hasOutlivedDrop:
-		p.Did = KeptPolling
+		p.Did = CutOff
 	}
 
 	return p
@@ -258,6 +262,16 @@ func beatWithoutPolling(ages []age, f *Features, longestPoll, late time.Duration
 
 		return !a.followsGap && a.poll-a.heartbeat >= late && f.Out.To.Sub(polled) >= late && lastedUntilDrop
 	})
+}
+
+// lostHeartbeatsBeforeDrop reports whether a member that went after one session had sent its last heartbeat well before.
+// Without a network, a synchronous commit holds up the next poll too, and the first heartbeats still count as sent. At a
+// poll timeout they go on until the member leaves, unless it is static.
+func lostHeartbeatsBeforeDrop(ages []age, f *Features) bool {
+	isStale := func(a age) bool {
+		return a.at.After(f.Out.From) && f.Out.From.Sub(a.at.Add(-a.heartbeat)) >= clearDelay
+	}
+	return !f.Static && f.AtSession == Due && slices.ContainsFunc(ages, isStale)
 }
 
 // wasInPollAtDrop reports whether a poll was overdue at a scrape next to the drop.

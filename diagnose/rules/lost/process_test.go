@@ -27,7 +27,7 @@ func TestWhatAProcessDid(t *testing.T) {
 	}{
 		"no metrics":                        {nil, nil, ""},
 		"only another client's":             {polls{"other": pollingEvery(500)}, nil, ""},
-		"short polls":                       {polls{"orders-a": pollingEvery(500)}, nil, KeptPolling},
+		"short polls":                       {polls{"orders-a": pollingEvery(500)}, nil, CutOff},
 		"a poll shorter than its session":   {polls{"orders-a": pollingEvery(30_000)}, nil, ""},
 		"a poll as long as its session":     {polls{"orders-a": pollingEvery(42_000)}, nil, Froze},
 		"a gap in its scrapes":              {synthetic.FrozenPolls(ago(179), synthetic.T0), nil, Froze},

@@ -56,7 +56,7 @@ var reasons = []Reason{
 	}},
 	{diagnose.SessionTimeout, ReasonNetwork, diagnose.ClientUnreachable, "it went on polling, or logged failed connections", func(f *Features) bool {
 		isNewProcess := f.IsBack() && f.UsedOldID == no // its metrics may be its successor's
-		return (f.Process.Did == KeptPolling && !isNewProcess) || f.said(LostConnection)
+		return (f.Process.Did == CutOff && !isNewProcess) || f.said(LostConnection)
 	}},
 	{diagnose.SessionTimeout, "", diagnose.ClientUnreachable, "its log shows that it ran, and that nothing answered", says(RanOn)},
 	{diagnose.SessionTimeout, "", diagnose.ProcessGone, "it came back as a new process: its old member id wasn't used again", func(f *Features) bool {

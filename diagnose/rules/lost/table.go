@@ -107,7 +107,7 @@ var table = []Row{
 		return f.Process.Did == StoppedPolls && f.SentLeave == no && f.Rebalance.Known && f.Process.LongestStall >= f.Rebalance.Duration
 	}},
 	{diagnose.SessionTimeout, Measured, "its own metrics show that its heartbeats stopped", func(f *Features) bool {
-		stopped := f.Process.Did == Froze || f.Process.Did == Collected || f.Process.Did == KeptPolling
+		stopped := f.Process.Did == Froze || f.Process.Did == Collected || f.Process.Did == CutOff
 		return stopped && (f.mayHaveExpired() || (f.AtSession == Due && f.AtPoll != Due))
 	}},
 	{diagnose.SessionTimeout, Measured, "somebody found a gap, failed requests or a restart in its log", func(f *Features) bool {
