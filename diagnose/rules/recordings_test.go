@@ -176,3 +176,15 @@ func TestACommitThatTheNetworkBlocksIsNoPollTimeout(t *testing.T) {
 		}
 	}
 }
+
+// A pod is killed for the second time, in a rebalance, and is back before its old session has run out. The gap in its
+// scrapes is as long as a session.
+func TestAProcessThatStartedAnewDidNotFreeze(t *testing.T) {
+	diagnosis := classifyRecording(t, "killed-again-in-rebalance", func(*diagnose.Evidence) {})
+
+	for _, finding := range diagnosis.Findings {
+		if !finding.Class.Is(diagnose.ProcessDied) {
+			t.Errorf("%s: %s", finding.Class, finding.Headline)
+		}
+	}
+}

@@ -176,10 +176,10 @@ func (g *Group) readClient(client *diagnose.Client, f *Features, isOnlyOne bool)
 	return p
 }
 
-// findRestart finds a new process that started after a member had stalled. If the old one was scraped after that, it
-// hung and didn't die.
+// findRestart finds a new process that started after a member had stalled, or while its session was running out. If the
+// old one was scraped after that, it hung and didn't die.
 func findRestart(client *diagnose.Client, f *Features, around timeline.Span) (started time.Time, found bool) {
-	if f.Stall.Min < slack || f.SentLeave == yes {
+	if f.SentLeave == yes {
 		return started, false
 	}
 
@@ -189,7 +189,8 @@ func findRestart(client *diagnose.Client, f *Features, around timeline.Span) (st
 	for i := 1; i < len(starts); i++ {
 		started = time.UnixMilli(int64(starts[i].V * 1000)).UTC()
 		if starts[i].V-starts[i-1].V > slack.Seconds() && started.After(around.From) && started.Before(cmp.Or(f.Back.At, around.To)) {
-			return started, !starts[i-1].T.After(stoppedBy.Add(slack))
+			sentNoLeave := f.AtSession == Due && started.Before(f.Out.From)
+			return started, (f.Stall.Min >= slack || sentNoLeave) && !starts[i-1].T.After(stoppedBy.Add(slack))
 		}
 	}
 
