@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
@@ -358,6 +359,7 @@ func (c *Case) followAlert(r *Reading, diagnosis *diagnose.Diagnosis, blind Blin
 	case hasCause && c.findsOnlyTheEnd(finding), wasHeldUp && finding.Urgency == diagnose.NothingToDo:
 		episode.Ended = cmp.Or(episode.Ended, now)
 	case hasCause && lacksEvidence && cause.Subject == c.Subject.String():
+	case eviction.IsUnexplained(cause) && !finding.Class.Decides() && !eviction.IsLoss(finding): // the loss has only left the window
 	case episode.Ended.IsZero(), c.isAlerting(), isBrieflyAway(finding):
 		episode.Ended = time.Time{}
 		c.name(diagnosis, now)

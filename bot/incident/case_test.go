@@ -290,6 +290,18 @@ func TestAnAlertWhoseEndIsNeverDeliveredEndsOnceAlertmanagerHasTwiceNotListedIt(
 	equal(t, "phase after two", r.threadOf(orders).Phase, Resolved)
 }
 
+func TestAnAlertsCardKeepsALossThatHasLeftTheWindow(t *testing.T) {
+	r := newRig(t)
+	lost := r.now
+	r.set(orders, evicted(diagnose.Undecided, lost, 1, 0))
+	r.fire(orders)
+	r.run(10 * time.Minute)
+
+	r.set(orders, trouble{class: diagnose.Undecided, urgency: diagnose.UrgencyUnknown})
+	r.run(15 * time.Minute)
+	equal(t, "the card's loss", r.threadOf(orders).Cause().Dropout().At.Unix(), lost.Unix())
+}
+
 func TestACaseWhoseFirstCheckFailsIsNotCheckedEverySecond(t *testing.T) {
 	for name, prepare := range map[string]func(*rig){
 		"alone in its thread": func(r *rig) { r.fire(billing) },
