@@ -62,7 +62,14 @@ func BuildCard(view View) richtext.Message {
 	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
 		card.Next = prefixStep(timing, card.Next)
 	}
-	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.History.Stage.isWell() && eviction.IsTold(finding)
+
+	// The step about a consumer's log tells which button to press, and the card has none of those.
+	defersLogQuestion := view.defersQuestion() && view.Step.ID == eviction.StepLogQuestion
+	if defersLogQuestion && len(card.Next) > 0 {
+		card.Next = richtext.JoinSentences(card.Next, richtext.T("The buttons are under More."))
+	}
+
+	hasOnlyToWait := (len(card.Next) == 0 || defersLogQuestion) && view.isCheckingFix() && !view.History.Stage.isWell() && eviction.IsTold(finding)
 	awaitsChange := view.withholdsStep() || hasOnlyToWait
 	if awaitsChange {
 		card.Next, card.Step = describeWait(view), nil

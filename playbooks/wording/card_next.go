@@ -132,6 +132,10 @@ func isBrief(text richtext.Rich) bool {
 // describeTiming returns the words before a step that isn't for now, because the trouble is over or the step before
 // it may still work. It is empty for any other step.
 func describeTiming(view View) string {
+	if view.Step != nil && slices.Contains(StepsAwaitingChange, view.Step.ID) {
+		return ""
+	}
+
 	if (view.History.Stage.hasRecovered() && view.wasOnlyRestarted()) || view.mayHaveAppliedStep() {
 		return "if its last restart brought no fix, "
 	}
