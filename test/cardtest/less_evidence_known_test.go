@@ -12,6 +12,9 @@ var knownToMislead = map[string][]string{
 		"seed-2/java-frozen-coordinator/full+log without earlier snapshots",
 		"seed-2/java-frozen-coordinator/full+log without Prometheus",
 	},
+	"A commit that the network blocks ends the polls before the heartbeats, and only the time of the drop shows that.": {
+		"cut-off-in-commit without earlier snapshots",
+	},
 	"Without commits a hang looks like a slow batch, whose first step warns of a restart.": {
 		"poll-interval/restarted-hang-inherited without the offsets topic",
 		"seed-1/kafkajs-hang-idle-broker/full without the offsets topic",

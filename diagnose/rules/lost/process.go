@@ -265,14 +265,14 @@ func beatWithoutPolling(ages []age, f *Features, longestPoll, late time.Duration
 	})
 }
 
-// lostHeartbeatsBeforeDrop reports whether a member that went after one session had sent its last heartbeat well before.
+// lostHeartbeatsBeforeDrop reports whether a member had sent its last heartbeat well before its session can have run out.
 // Without a network, a synchronous commit holds up the next poll too, and the first heartbeats still count as sent. At a
 // poll timeout they go on until the member leaves, unless it is static.
 func lostHeartbeatsBeforeDrop(ages []age, f *Features) bool {
 	isStale := func(a age) bool {
 		return a.at.After(f.Out.From) && f.Out.From.Sub(a.at.Add(-a.heartbeat)) >= clearDelay
 	}
-	return !f.Static && f.AtSession == Due && slices.ContainsFunc(ages, isStale)
+	return !f.Static && f.AtSession != TooLong && slices.ContainsFunc(ages, isStale)
 }
 
 // wasInPollAtDrop reports whether a poll was overdue at a scrape next to the drop.
