@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// ReadTitle is [ReadTitle] for the present.
+// ReadTitle returns the title that an incident's card has now. The incident must not be a list.
 func (w *Writer) ReadTitle(state incident.State) wording.Title { return ReadTitle(state, w.Now()) }
 
 // ReadUrgency returns the urgency that an incident's card shows.

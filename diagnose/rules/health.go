@@ -42,6 +42,7 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 // open does so if any of them would.
 func canProduce(f *facts.Facts, rules []facts.Rule, finding diagnose.Finding, subject string, sign diagnose.Sign) bool {
 	isOnSubject := finding.Subject == subject
+	isUnexplainedLoop := func() bool { return eviction.IsUnexplained(finding) && finding.Dropout().Period > 0 }
 
 	if f.SubjectGroup(subject) != nil {
 		switch {
@@ -52,7 +53,7 @@ func canProduce(f *facts.Facts, rules []facts.Rule, finding diagnose.Finding, su
 			return false
 		case isHarmless(finding) && sign.Kind != diagnose.SignChurn:
 			return false
-		case isOnSubject && eviction.IsUnexplained(finding) && finding.Dropout().Period > 0 && sign.Kind == diagnose.SignStalled:
+		case isOnSubject && sign.Kind == diagnose.SignStalled && isUnexplainedLoop():
 			// Whatever its trigger, a loop of evictions stalls the group between two of them.
 			return true
 		}

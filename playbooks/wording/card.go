@@ -69,7 +69,9 @@ func BuildCard(view View) richtext.Message {
 		card.Next = richtext.JoinSentences(card.Next, richtext.T("The buttons are under More."))
 	}
 
-	hasOnlyToWait := (len(card.Next) == 0 || defersLogQuestion) && view.isCheckingFix() && !view.History.Stage.isWell() && eviction.IsTold(finding)
+	lacksStep := len(card.Next) == 0 || defersLogQuestion
+	awaitsEndOfEvictions := view.isCheckingFix() && !view.History.Stage.isWell() && eviction.IsTold(finding)
+	hasOnlyToWait := lacksStep && awaitsEndOfEvictions
 	awaitsChange := view.withholdsStep() || hasOnlyToWait
 	if awaitsChange {
 		card.Next, card.Step = describeWait(view), nil

@@ -102,7 +102,7 @@ func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgen
 		return describeUnknownUrgency(view, finding)
 	case isUnknown && view.Trouble != "" && len(view.Alerts) > 0:
 		return urgencyUnknown
-	case mayCatchUp && eviction.IsTold(finding): // its step is due in any case, and the rates give no forecast yet
+	case mayCatchUp && eviction.IsTold(finding): // the step against an eviction is due whatever the lag does
 		return usual
 	case mayCatchUp:
 		return "Wait until " + say.Clock(view.History.Present.CatchUpBy) + ": it may catch up"

@@ -307,7 +307,9 @@ func (g *Group) forgetLeftOvers() {
 	// These say whether a member with partitions went, by the record that shows it and by its last listing.
 	droppedOwner, listedOwner := map[int]bool{}, map[int]bool{}
 	var timedOut []time.Time
-	for _, l := range g.all { // a left-over stays one when the eviction that showed it leaves the window
+
+	// Losses from before the window count too, or a left-over id would turn into an eviction as the window moves on.
+	for _, l := range g.all {
 		droppedOwner[l.record] = droppedOwner[l.record] || len(l.Member.Partitions) > 0
 		listedOwner[l.last] = listedOwner[l.last] || len(l.Member.Partitions) > 0
 		if l.Is(diagnose.RebalanceTimeout) {
@@ -334,8 +336,9 @@ func (g *Group) forgetLeftOvers() {
 		joinedInWait := hasStoredEviction && g.Listings[l.first].State == diagnose.GroupPreparingRebalance
 
 		wasNeverAssigned := len(l.Member.Partitions) == 0 && l.Assigned.IsZero()
-		gaveUpJoin := (hasStoredEviction || listedOwner[l.last]) && wasNeverAssigned && l.wasSwapped() && l.AtRebalance == Due
-		gaveUpJoin = gaveUpJoin || (joinedAtTimeout && l.MayBeAbandoned)
+		hasEvictionToTell := hasStoredEviction || listedOwner[l.last]
+		rejoinedAtTimeout := wasNeverAssigned && l.wasSwapped() && l.AtRebalance == Due
+		gaveUpJoin := (hasEvictionToTell && rejoinedAtTimeout) || (joinedAtTimeout && l.MayBeAbandoned)
 
 		return (wentWithOwner && wasNeverAssigned) || gaveUpJoin || ((joinedAtTimeout || joinedInWait) && l.first > 0 && g.hasTwin(l.Departure))
 	})

@@ -61,7 +61,9 @@ var rivals = []rival{
 		return when(!f.AwaitedLeader, "nothing points to a rebalance that waited for its leader")
 	}},
 	{diagnose.CoordinatorTrouble, "nothing shows whether its coordinator was well", func(f *Features) string {
-		hasOwnTrouble := f.Coordinator.Trouble == "" && (f.ended() || f.said(WokeLate) || (f.Process.Did != "" && f.Process.Did != CutOff))
+		metricsBlameProcess := f.Process.Did != "" && f.Process.Did != CutOff
+		hasOwnTrouble := f.Coordinator.Trouble == "" && (f.ended() || f.said(WokeLate) || metricsBlameProcess)
+
 		return cmp.Or(excludeExpiry(f), when((f.Coordinator.Served && !f.droppedAllBriefly()) || hasOwnTrouble, "its coordinator went on serving others"))
 	}},
 	{diagnose.RemovedByAdmin, "a member that somebody removes goes without a pause too", func(f *Features) string {

@@ -265,9 +265,9 @@ func beatWithoutPolling(ages []age, f *Features, longestPoll, late time.Duration
 	})
 }
 
-// lostHeartbeatsBeforeDrop reports whether a member had sent its last heartbeat well before its session can have run out.
-// Without a network, a synchronous commit holds up the next poll too, and the first heartbeats still count as sent. At a
-// poll timeout they go on until the member leaves, unless it is static.
+// lostHeartbeatsBeforeDrop reports whether a member's heartbeats had ended well before its drop, which tells a failed
+// network from a poll timeout. Both stop the polls, because a synchronous commit blocks without a network. But at a poll
+// timeout a dynamic member sends heartbeats until it leaves the group.
 func lostHeartbeatsBeforeDrop(ages []age, f *Features) bool {
 	isStale := func(a age) bool {
 		return a.at.After(f.Out.From) && f.Out.From.Sub(a.at.Add(-a.heartbeat)) >= clearDelay

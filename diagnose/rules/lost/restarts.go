@@ -96,7 +96,7 @@ func (w *restartWalk) visit(l *Loss) {
 		}
 	case l.HostGoesOn:
 		w.lastRestart, w.faultMovesHosts = time.Time{}, false
-	case hasNewHost && l.wentAmidTrouble() && !l.ranOutItsTimer(hasNewHost): // such a process lives on until it is restarted
+	case hasNewHost && l.wentAmidTrouble() && !l.ranOutItsTimer(hasNewHost): // a process outlives a poll or rebalance timeout
 		w.faultMovesHosts = true
 	}
 }

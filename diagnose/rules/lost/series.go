@@ -66,7 +66,9 @@ func (l *Loss) repeats(earlier *Loss) bool {
 	}
 
 	// A process that a rollout replaced was stopped, so its session says nothing of the trouble before or after it.
-	if earlier.expiredInRollout() || l.expiredInRollout() || (earlier.RolledOut && !earlier.lived() && earlier.Row.Support == Open) {
+	earlierWasStopped := earlier.wasReplacedByRollout() && (earlier.Row.Cause == diagnose.SessionTimeout || earlier.Row.Support == Open)
+	laterWasStopped := l.wasReplacedByRollout() && l.Row.Cause == diagnose.SessionTimeout
+	if earlierWasStopped || laterWasStopped {
 		return false
 	}
 
@@ -86,9 +88,7 @@ func (l *Loss) repeats(earlier *Loss) bool {
 	return l.previous == earlier || wasBack || l.Out.To.Add(-l.Stall.Max).Sub(earlier.Out.To) <= firstCommitDelay
 }
 
-func (l *Loss) expiredInRollout() bool {
-	return l.RolledOut && !l.lived() && l.Row.Cause == diagnose.SessionTimeout
-}
+func (l *Loss) wasReplacedByRollout() bool { return l.RolledOut && !l.lived() }
 
 // shareTrigger gives a series the trigger with the best support, and among equals the commonest and then the newest.
 // What earlier checks have stored counts first, so that the headline stays as old evictions leave the window. A loss
