@@ -269,10 +269,21 @@ func beatWithoutPolling(ages []age, f *Features, longestPoll, late time.Duration
 // network from a poll timeout. Both stop the polls, because a synchronous commit blocks without a network. But at a poll
 // timeout a dynamic member sends heartbeats until it leaves the group.
 func lostHeartbeatsBeforeDrop(ages []age, f *Features) bool {
+	overdue := max(clearDelay, findOverdueHeartbeat(ages))
 	isStale := func(a age) bool {
-		return a.at.After(f.Out.From) && f.Out.From.Sub(a.at.Add(-a.heartbeat)) >= clearDelay
+		return a.at.After(f.Out.From) && f.Out.From.Sub(a.at.Add(-a.heartbeat)) >= overdue
 	}
 	return !f.Static && f.AtSession != TooLong && slices.ContainsFunc(ages, isStale)
+}
+
+// findOverdueHeartbeat returns the age from which a heartbeat is unusually old for a client, whose interval is unknown.
+func findOverdueHeartbeat(ages []age) time.Duration {
+	if len(ages) == 0 {
+		return 0
+	}
+
+	median := slices.SortedFunc(slices.Values(ages), func(a, b age) int { return cmp.Compare(a.heartbeat, b.heartbeat) })[len(ages)/2]
+	return 3 * median.heartbeat
 }
 
 // wasInPollAtDrop reports whether a poll was overdue at a scrape next to the drop.
@@ -282,14 +293,14 @@ func wasInPollAtDrop(client *diagnose.Client, f *Features, late, interval time.D
 
 // findStaleHeartbeat returns the age of an overdue heartbeat near the drop, while the client went on polling.
 func findStaleHeartbeat(ages []age, f *Features, late time.Duration) (stale time.Duration) {
-	if len(ages) == 0 || f.SentLeave == yes {
+	if f.SentLeave == yes {
 		return 0
 	}
 
-	usual := slices.SortedFunc(slices.Values(ages), func(a, b age) int { return cmp.Compare(a.heartbeat, b.heartbeat) })[len(ages)/2]
+	overdue := max(late, findOverdueHeartbeat(ages))
 	for _, a := range ages {
 		isNearDrop := a.at.Add(-a.heartbeat).Before(f.Out.To) && f.Out.From.Sub(a.at) < DefaultSession
-		if isNearDrop && a.poll < late && a.heartbeat >= max(late, 3*usual.heartbeat) {
+		if isNearDrop && a.poll < late && a.heartbeat >= overdue {
 			stale = max(stale, a.heartbeat)
 		}
 	}

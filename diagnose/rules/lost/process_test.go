@@ -82,3 +82,29 @@ func TestOnlyAProcessThatIsTiedToTheMemberCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestHeartbeatsWithinTheirIntervalHaveNotEnded(t *testing.T) {
+	for name, c := range map[string]struct {
+		usualAges  []time.Duration
+		beforeDrop time.Duration
+		want       bool
+	}{
+		"every 3 s, and none for 20 s":  {[]time.Duration{0, 1, 2}, 20, true},
+		"every 15 s":                    {[]time.Duration{2, 7, 12}, 14, false},
+		"every 25 s":                    {[]time.Duration{4, 12, 20}, 24, false},
+		"every 15 s, and none for 40 s": {[]time.Duration{2, 7, 7, 12}, 40, true},
+	} {
+		var ages []age
+		for i, usual := range c.usualAges {
+			ages = append(ages, age{at: ago(400 - 30*float64(i)), heartbeat: usual * time.Second})
+		}
+		ages = append(ages, age{at: ago(130), heartbeat: (c.beforeDrop + 5) * time.Second})
+
+		features := Features{}
+		features.Out = exactly(ago(135))
+
+		if got := lostHeartbeatsBeforeDrop(ages, &features); got != c.want {
+			t.Errorf("%s: %t, want %t", name, got, c.want)
+		}
+	}
+}
