@@ -58,9 +58,9 @@ func (d Departures) ListLatestEvictions() Departures {
 	return evictions
 }
 
-// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows: one and a half times its
-// longest pause after the last one, and at least five minutes. It is zero without a loop, and once a restart has
-// followed. So only news can move it: an eviction, or a restart.
+// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows: twice its longest pause
+// after the last one, and at least five minutes. It is zero without a loop, and once a restart has followed. So only
+// news can move it: an eviction, or a restart.
 func (d Departures) FindLoopEnd() time.Time {
 	const shortestWatch = 5 * time.Minute
 
@@ -81,7 +81,7 @@ func (d Departures) FindLoopEnd() time.Time {
 		longestPause = max(longestPause, evictions[i].First.Sub(evictions[i-1].Last))
 	}
 
-	return last.Add(max(shortestWatch, longestPause*3/2+time.Minute))
+	return last.Add(max(shortestWatch, 2*longestPause))
 }
 
 // Cause is the cause that names a loop of evictions.

@@ -22,7 +22,7 @@ func TestALoopEndsOnlyWithTimeOrARestart(t *testing.T) {
 		"one eviction":               {Departures{evicted(0)}, time.Time{}},
 		"two that went together":     {Departures{evicted(0), evicted(5)}, time.Time{}},
 		"a fast loop":                {Departures{evicted(0), evicted(40), evicted(80)}, at(80 + 300)},
-		"a slow loop":                {Departures{evicted(0), evicted(400), evicted(700)}, at(700 + 600 + 60)},
+		"a slow loop":                {Departures{evicted(0), evicted(400), evicted(700)}, at(700 + 800)},
 		"a clean leave amid a loop":  {Departures{evicted(0), evicted(40), went(diagnose.DepartureLeft, 50)}, at(40 + 300)},
 		"a restart":                  {Departures{evicted(0), evicted(40), went(diagnose.DepartureRestarted, 60)}, time.Time{}},
 		"a restart that didn't help": {Departures{evicted(0), went(diagnose.DepartureRestarted, 30), evicted(100)}, at(100 + 300)},
