@@ -31,10 +31,10 @@ type trial struct {
 }
 
 // counts are what the bot on this machine and Alertmanager count. here says that the bot is
-// on this machine.
+// on this machine, and overLimit counts the tests that got no thread because too many came.
 type counts struct {
-	here                     bool
-	refused, taken, failures int
+	here                                bool
+	refused, taken, overLimit, failures int
 }
 
 // TestAlert sends an alert to Alertmanager and waits for its thread in Slack. tell hears of
@@ -179,9 +179,15 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 	arrived := false
 	unread := error(nil)
 	for n := 0; ; n++ {
-		if now := t.count(ctx); !arrived && now.taken > t.before.taken {
+		switch now := t.count(ctx); {
+		case arrived:
+		case now.taken > t.before.taken:
 			arrived = true
 			tell(Result{About: "kafka-oncall", State: Fine, What: "had the alert after " + t.took()})
+		case now.overLimit > t.before.overLimit:
+			t.about = "kafka-oncall"
+			t.add(Fault, fmt.Sprintf("The bot has the alert, but gives only %d tests in ten minutes a thread", worker.TestsWithin), "Test again in ten minutes.")
+			return
 		}
 
 		for _, channel := range t.Bot.Channels() {
@@ -256,7 +262,8 @@ func (t *trial) count(ctx context.Context) counts {
 
 	return counts{
 		here: own.isFromBot(), refused: own.countRejectedWebhooks(),
-		taken:    own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "opened", "reason": "test"}),
-		failures: theirs.sum("alertmanager_notification_requests_failed_total", model.LabelSet{"integration": "webhook"}),
+		taken:     own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "opened", "reason": "test"}),
+		overLimit: own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "ignored", "reason": "too_many_threads"}),
+		failures:  theirs.sum("alertmanager_notification_requests_failed_total", model.LabelSet{"integration": "webhook"}),
 	}
 }

@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -64,5 +66,29 @@ func TestTestAlertLeavesNothingFiring(t *testing.T) {
 				t.Log("\n" + out)
 			}
 		})
+	}
+}
+
+func TestTestAlertNamesTheBotsLimit(t *testing.T) {
+	t.Parallel()
+	var sent atomic.Int32
+
+	bot := http.NewServeMux()
+	bot.HandleFunc("GET /metrics", func(rw http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(rw, "kafka_oncall_alerts_total{decision=\"ignored\",reason=\"too_many_threads\"} %d\n", sent.Load())
+	})
+
+	alertmanager := http.NewServeMux()
+	alertmanager.HandleFunc("POST /api/v2/alerts", func(http.ResponseWriter, *http.Request) { sent.Add(1) })
+	alertmanager.HandleFunc("GET /api/v2/status", func(rw http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(rw).Encode(map[string]any{"config": map[string]string{"original": worldRouting}})
+	})
+
+	w := newWorld(t)
+	w.edit("listen: LISTEN", "listen: PROMADDR")
+	w.prometheus, w.alertmanager = bot, alertmanager
+
+	if out, code := w.run(t.Context(), "test-alert"); code != 1 || !strings.Contains(out, "only 5 tests in ten minutes") {
+		t.Errorf("exit code %d:\n%s", code, out)
 	}
 }
