@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -210,10 +211,9 @@ func (l *Losses) followMissing(r *Reading) {
 	}
 }
 
-// findCalmNeeded returns how long after its last eviction a group's trouble may count as over. A loop must have
-// missed its turn twice.
+// findCalmNeeded returns how long after its last eviction a group's trouble may count as over.
 func (l *Losses) findCalmNeeded() time.Duration {
-	return max(calmAfterEviction+shortestRecovery, min(2*l.Gap, time.Hour))
+	return max(calmAfterEviction+shortestRecovery, eviction.FindQuietNeeded(l.Gap))
 }
 
 // findGrace returns how long after a deploy an eviction may still be that of an old consumer. Such a consumer stays a

@@ -58,9 +58,12 @@ func (d Departures) ListLatestEvictions() Departures {
 	return evictions
 }
 
-// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows: twice its longest pause
-// after the last one, and at least five minutes. It is zero without a loop, and once a restart has followed. So only
-// news can move it: an eviction, or a restart.
+// FindQuietNeeded returns how long a loop must go without an eviction to be over: it has to miss its turn twice.
+func FindQuietNeeded(longestPause time.Duration) time.Duration { return min(2*longestPause, time.Hour) }
+
+// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows, which is at least five
+// minutes after the last one. It is zero without a loop, and once a restart has followed. So only news can move it: an
+// eviction, or a restart.
 func (d Departures) FindLoopEnd() time.Time {
 	const shortestWatch = 5 * time.Minute
 
@@ -81,7 +84,7 @@ func (d Departures) FindLoopEnd() time.Time {
 		longestPause = max(longestPause, evictions[i].First.Sub(evictions[i-1].Last))
 	}
 
-	return last.Add(max(shortestWatch, 2*longestPause))
+	return last.Add(max(shortestWatch, FindQuietNeeded(longestPause)))
 }
 
 // Cause is the cause that names a loop of evictions.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -28,7 +29,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 		Facts: []diagnose.Fact{diagnose.FactTime("dropped_at", evicted), {Name: "loop_seconds", Number: 600}},
 	}
 	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, History: History{Stage: StageUnhealthy}, StepsDone: []richtext.Rich{richtext.T("anna did it")}}
-	if said := describeWatch(v, f); !strings.Contains(said, "until "+say.Clock(evicted.Add(16*time.Minute))) {
+	if said := describeWatch(v, f); !strings.Contains(said, "until "+say.Clock(evicted.Add(21*time.Minute))) {
 		t.Errorf("it says %q", said)
 	}
 	if said := askAbout(v, "did the fix work?").Text; !strings.Contains(said, "Too early to tell: the last eviction") {
@@ -46,6 +47,27 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 func TestAlsoLineDoesNotRepeatTheHeadline(t *testing.T) {
 	lost := diagnose.Finding{Class: diagnose.ProcessGone, Family: diagnose.FamilyEvictionTrigger, Subject: "group a", Urgency: diagnose.ActNow}
 	if got := buildAlsoLine(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
+		t.Errorf("it says %q", got)
+	}
+}
+
+func TestAStepThatOnlyWaitsIsNotPutOff(t *testing.T) {
+	step := richtext.StepView{Do: richtext.T("Wait for the new limit")}
+	v := sentences(diagnose.PollInterval, "group a", "Group a lost a consumer", "", step)
+	v.Checking, v.Step.ID, v.Step.Safety = true, "wait-for-the-new-limit", richtext.Look
+
+	if got := Card(v).Next.String(); got != "wait for the new limit." {
+		t.Errorf("it says %q", got)
+	}
+}
+
+func TestAGreenCardSaysWhereTheAnswersToItsStepAre(t *testing.T) {
+	step := richtext.StepView{Do: richtext.T("Read its log")}
+	v := sentences(diagnose.SessionTimeout, "group a", "Group a lost a consumer", "", step)
+	v.Step.ID, v.Step.Question = eviction.StepLogQuestion, &richtext.Question{}
+	v.IncidentID, v.Phase, v.History = "1", PhaseResolved, History{Stage: StageOver, Past: Past{Recovered: v.now()}}
+
+	if got := Card(v).Next.String(); !strings.HasSuffix(got, "The buttons are under More.") {
 		t.Errorf("it says %q", got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 // History is what a card knows of an incident over time, which no single diagnosis tells.
@@ -192,9 +193,11 @@ func awaitsEviction(view View, finding diagnose.Finding) bool {
 	return len(view.StepsDone) > 0 && readsBetweenEvictions(view.History, finding)
 }
 
-// findLoopEnd returns when a loop of evictions counts as ended if no other follows: after one and a half periods, and
-// a minute for the check that notices.
-func findLoopEnd(last diagnose.Dropout) time.Time { return last.At.Add(last.Period*3/2 + time.Minute) }
+// findLoopEnd returns when a loop of evictions counts as ended if no other follows. It allows a minute for the check
+// that notices.
+func findLoopEnd(last diagnose.Dropout) time.Time {
+	return last.At.Add(eviction.FindQuietNeeded(last.Period) + time.Minute)
+}
 
 // wentOnWithoutMember reports whether others took over from a member that hadn't returned. A group
 // that lost its last member is only well again once one is back.
