@@ -91,6 +91,17 @@ func TestAGroupWhoseOldestRecordStillWaitsHasNotRecovered(t *testing.T) {
 	equal(t, "is in trouble", r.caseOf(orders).IsInTrouble(), false)
 }
 
+func TestARebalanceEndsNoOutageWhileAPartitionStandsStill(t *testing.T) {
+	for isResting, want := range map[bool]diagnose.Urgency{true: diagnose.ActNow, false: diagnose.Today} {
+		r := newRig(t)
+		r.begin(orders, hung)
+
+		r.set(orders, trouble{sign: diagnose.SignUnsettled, isResting: isResting})
+		r.run(2 * time.Minute)
+		r.wantCause(orders, diagnose.SlowBatch, want)
+	}
+}
+
 func TestAStepGoesWhenItsFindingDoes(t *testing.T) {
 	r := newRig(t)
 	r.begin(orders, stuck)

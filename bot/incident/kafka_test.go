@@ -30,6 +30,8 @@ type trouble struct {
 	offline int
 	// isUnmeasured says that the group's offsets can't be read.
 	isUnmeasured bool
+	// isResting says that a partition gets no commits, whatever the sign.
+	isResting bool
 	// headline and past replace the class's own words.
 	headline, past string
 }
@@ -159,12 +161,17 @@ func (k kafka) diagnoseGroup(result *Result, isLeaderless bool) {
 	if t.hasStopped() {
 		t.wait = diagnosis.At.Sub(t.since)
 		t.lag = 10 * (1 + int64(t.wait.Seconds()))
+	}
+	if t.hasStopped() || t.isResting {
 		result.Traits.Resting = []diagnose.TopicPartition{partition}
 	}
 
 	health := diagnose.Health{Subject: subject.String(), State: diagnose.Healthy}
 	if t.sign != "" {
 		health.State = diagnose.Unhealthy
+		if t.sign == diagnose.SignUnsettled {
+			health.State = diagnose.HealthUnknown
+		}
 		health.Signs = []diagnose.Sign{{
 			Kind: t.sign, State: health.State, Since: t.since, Count: 1, Partial: t.isPartial, Partition: partition,
 		}}

@@ -77,7 +77,10 @@ func (s *Stop) follow(r *Reading) {
 	// or a restart would hide a blocked partition.
 	awaitsTurn := r.Sign.QueuedCount > 0 && r.At.Sub(s.Seen) >= timeline.MinStallTimeout
 
-	if (hasProgressed || awaitsTurn) && !r.mayHaveStopped() {
+	// A rebalance only puts off the verdict on a partition that still gets no commits.
+	mayHideStall := r.Sign.Kind == diagnose.SignUnsettled && len(r.Traits.Resting) > 0
+
+	if (hasProgressed || awaitsTurn) && !r.mayHaveStopped() && !mayHideStall {
 		s.Resumed, s.Partitions, s.Moves = r.At, nil, 0
 	}
 }
