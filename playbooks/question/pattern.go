@@ -21,6 +21,7 @@ var wordSets = strings.NewReplacer(
 	"HEALTHY", "(ok|okay|fine|good|healthy|alright|well|normal|stable)",
 	"HIT", "(affected|impacted|hit|hurt|involved|suffering)",
 	"RESTART", "(restart|restarting|reboot|rebooting|bounce|bouncing|kick|kicking|recycle|cycle|kill|killing|redeploy|redeploying|roll|start|starting)",
+	"STOP", "(stop|stopping|shut down|shutting down|take down|taking down|patch|patching|upgrade|upgrading|update|drain|lose|losing)",
 	"ADD", "(add|adding|more|extra|another|additional|increase|increasing|raise|raising|bump|bumping|double|doubling|scale|scaling|grow|expand|extend|enlarge|bigger|resize)",
 	"DELETE", "(delete|deleting|remove|removing|drop|purge|purging|wipe|nuke|truncate|recreate|rm|clear|clean)",
 	"READS", "(reads?|reading|consumes?|consuming|subscribes?|subscribed|uses?|using)",

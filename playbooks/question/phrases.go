@@ -246,9 +246,10 @@ var remedies = []struct {
 	{diagnose.RemedyMoveLeaders, compile("(move|moving|rebalance|elect) ~ (leaders?|leadership|partitions|cluster)|reassign|reassignment|leader election|fail.?over")},
 	{diagnose.RemedyRestartOtherBrokers, compile("RESTART ~ (brokers|cluster|kafka|(other|another) broker)|rolling restart$")},
 	{diagnose.RemedyRestartBroker, compile("RESTART ~ (broker|named_broker)|broker (restart|reboot|bounce)|bring ~ (broker|named_broker)",
-		"(stop|stopping|shut down|shutting down|take down|taking down|patch|patching|drain|lose|losing) (a broker|named_broker)|(take|taking|shut) named_broker (down|offline|out)",
+		"STOP (a broker|named_broker)|(take|taking|shut) named_broker (down|offline|out)",
 		"named_broker ~ (be (restarted|rebooted|bounced|stopped|taken down)|to (restart|reboot|bounce|stop))|(if|when|while|once|without) named_broker( (goes|went|is|was|were|dies|died|fails|failed|stops|stopped|restarts|restarted|down|offline|away))*")},
-	{diagnose.RemedyRestartController, compile("RESTART ~ (controllers?|zookeeper|zk)")},
+	{diagnose.RemedyRestartController, compile("RESTART ~ (active )?(controllers?|zookeeper|zk)|STOP (the |a )?(active )?controllers?",
+		"(take|taking|shut) (the |a )?(active )?controller (down|offline|out)")},
 	{diagnose.RemedyRestartProducer, compile("RESTART ~ producers?")},
 	{diagnose.RemedyRestartTask, compile("RESTART ~ (tasks?|connectors?)")},
 	{diagnose.RemedyRestartWorker, compile("RESTART ~ (connect|connect worker)")},
@@ -305,6 +306,9 @@ var (
 	atOnce = compile("at once|same time|together|simultaneously|in parallel")
 	// imagines turns a lookup into a question about what isn't so yet.
 	imagines = compile("if|would|will|going to")
+	// asksLeave begins a question about doing something, unless that is only to look.
+	asksLeave = compile("^(can|could|may|should|shall) WE")
+	onlyLooks = compile("WE (see|get|have|list|check|know|find|view|look)")
 	// adverbs may stand anywhere in a lookup.
 	adverbs = compile("right now|now|currently|at the moment|at present|please|exactly|actually|still|today|in total")
 	names   = compile("named_group|named_topic|named_broker")

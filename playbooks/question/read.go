@@ -35,7 +35,7 @@ func (c clause) isRemark() bool { return c.InThread && !c.isAsked() && states.Ma
 
 // Read finds the questions in a message.
 func Read(words []Word, place Place) Reading {
-	clauses := splitClauses(words, place)
+	clauses := splitClauses(dropListedHolders(words), place)
 	offersChoice := slices.ContainsFunc(clauses, func(c clause) bool { return c.followsOr })
 
 	// A remark beside a question needs no answer of its own.
@@ -95,6 +95,32 @@ func Read(words []Word, place Place) Reading {
 	}
 
 	return reading.settle(isAllRead)
+}
+
+// holders are the words for what reads a partition. One answer names them all.
+var holders = strings.Fields("consumer member client instance host machine ip pod container")
+
+// dropListedHolders shortens "which consumer, host or pod" to "which consumer", so that it stays one clause.
+func dropListedHolders(words []Word) (kept []Word) {
+	isHolder := func(word Word) bool { return slices.Contains(holders, strings.TrimSuffix(word.Text, "s")) }
+
+	for i := 0; i < len(words); i++ {
+		last := len(kept) - 1
+		followsHolder := last > 0 && isHolder(kept[last]) && !kept[last].Asks && slices.Contains([]string{"which", "what"}, kept[last-1].Text)
+		joinsHolder := (words[i].Text == "or" || words[i].Text == "and") && i+1 < len(words) && isHolder(words[i+1])
+
+		switch {
+		case followsHolder && joinsHolder:
+			i++
+			kept[last].Ends, kept[last].Asks = words[i].Ends, words[i].Asks
+		case followsHolder && kept[last].Ends && isHolder(words[i]):
+			kept[last].Ends, kept[last].Asks = words[i].Ends, words[i].Asks
+		default:
+			kept = append(kept, words[i])
+		}
+	}
+
+	return kept
 }
 
 func splitClauses(words []Word, place Place) (clauses []clause) {
@@ -189,7 +215,7 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	reportsSymptom := !c.InThread && !c.isAsked() && isVague && (c.hasSymptom() || denies.matches(c.text) || c.addClasses(Question{}).Cause != "")
 
 	isUnanswerable := slices.ContainsFunc(found, func(q Question) bool { return q.Kind == Unknown })
-	isImagined := len(found) > 0 && found[len(found)-1].Kind.IsLookup() && imagines.matches(c.text)
+	isImagined := len(found) > 0 && c.asksBeyond(found[len(found)-1].Kind)
 
 	switch {
 	case reportsSymptom:
@@ -201,6 +227,13 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	}
 
 	return Reading{Sure: found}, isVague
+}
+
+// asksBeyond reports whether a clause has the words of a lookup, but asks about what isn't so yet. Only the answer about
+// protocols goes into a change.
+func (c clause) asksBeyond(kind Kind) bool {
+	proposesChange := asksLeave.matches(c.text) && !onlyLooks.matches(c.text) && kind != Protocol
+	return kind.IsLookup() && (imagines.matches(c.text) || proposesChange)
 }
 
 // match finds the phrases of a clause. An earlier one takes its words from the later ones.
