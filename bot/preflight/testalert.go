@@ -170,8 +170,12 @@ func (t *trial) taken(ctx context.Context) bool {
 // follow waits until the thread is there.
 func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result)) {
 	sender := slack.NewSender(t.Slack, slog.New(slog.DiscardHandler), nil)
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
+
+	// With a deadline, the limiter of Slack's requests would refuse the last one, which reads as a fault of Slack.
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := time.AfterFunc(wait, func() { cancel(context.DeadlineExceeded) })
+	defer timeout.Stop()
 
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
@@ -186,7 +190,7 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 			tell(Result{About: "kafka-oncall", State: Fine, What: "had the alert after " + t.took()})
 		case now.overLimit > t.before.overLimit:
 			t.about = "kafka-oncall"
-			t.add(Fault, fmt.Sprintf("The bot has the alert, but gives only %d tests in ten minutes a thread", worker.TestsWithin), "Test again in ten minutes.")
+			t.add(Fault, fmt.Sprintf("The bot has the alert, but posts only %d tests in ten minutes", worker.TestsWithin), "Test again in ten minutes.")
 			return
 		}
 
@@ -210,7 +214,7 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 
 		select {
 		case <-ctx.Done():
-			if errors.Is(ctx.Err(), context.Canceled) {
+			if !errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 				return // by Ctrl-C
 			}
 			t.stuck(context.WithoutCancel(ctx), arrived, unread)

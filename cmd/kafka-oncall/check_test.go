@@ -219,7 +219,7 @@ func (w *world) check() (string, int) {
 }
 
 // run runs any command that needs nothing but the configuration.
-func (w *world) run(ctx context.Context, command string) (string, int) {
+func (w *world) run(ctx context.Context, args ...string) (string, int) {
 	w.t.Helper()
 	slack, err := slackdouble.Start("127.0.0.1:0", w.slack)
 	if err != nil {
@@ -255,7 +255,7 @@ func (w *world) run(ctx context.Context, command string) (string, int) {
 		}
 	}
 	var out, errs bytes.Buffer
-	code := run(ctx, []string{command, "--config", w.write("config.yaml", config)}, strings.NewReader(""), &out, &errs, w.env)
+	code := run(ctx, append(args, "--config", w.write("config.yaml", config)), strings.NewReader(""), &out, &errs, w.env)
 	return out.String() + errs.String(), code
 }
 

@@ -69,26 +69,31 @@ func TestTestAlertLeavesNothingFiring(t *testing.T) {
 	}
 }
 
-func TestTestAlertNamesTheBotsLimit(t *testing.T) {
+func TestTestAlertSaysWhatTheBotDidWithIt(t *testing.T) {
 	t.Parallel()
-	var sent atomic.Int32
+	for labels, want := range map[string]string{
+		`decision="ignored",reason="too_many_threads"`: "posts only 5 tests in ten minutes",
+		`decision="opened",reason="test"`:              "The bot has the alert, and Slack doesn't show it",
+	} {
+		var sent atomic.Int32
 
-	bot := http.NewServeMux()
-	bot.HandleFunc("GET /metrics", func(rw http.ResponseWriter, _ *http.Request) {
-		_, _ = fmt.Fprintf(rw, "kafka_oncall_alerts_total{decision=\"ignored\",reason=\"too_many_threads\"} %d\n", sent.Load())
-	})
+		bot := http.NewServeMux()
+		bot.HandleFunc("GET /metrics", func(rw http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprintf(rw, "kafka_oncall_alerts_total{%s} %d\n", labels, sent.Load())
+		})
 
-	alertmanager := http.NewServeMux()
-	alertmanager.HandleFunc("POST /api/v2/alerts", func(http.ResponseWriter, *http.Request) { sent.Add(1) })
-	alertmanager.HandleFunc("GET /api/v2/status", func(rw http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(rw).Encode(map[string]any{"config": map[string]string{"original": worldRouting}})
-	})
+		alertmanager := http.NewServeMux()
+		alertmanager.HandleFunc("POST /api/v2/alerts", func(http.ResponseWriter, *http.Request) { sent.Add(1) })
+		alertmanager.HandleFunc("GET /api/v2/status", func(rw http.ResponseWriter, _ *http.Request) {
+			_ = json.NewEncoder(rw).Encode(map[string]any{"config": map[string]string{"original": worldRouting}})
+		})
 
-	w := newWorld(t)
-	w.edit("listen: LISTEN", "listen: PROMADDR")
-	w.prometheus, w.alertmanager = bot, alertmanager
+		w := newWorld(t)
+		w.edit("listen: LISTEN", "listen: PROMADDR")
+		w.prometheus, w.alertmanager = bot, alertmanager
 
-	if out, code := w.run(t.Context(), "test-alert"); code != 1 || !strings.Contains(out, "only 5 tests in ten minutes") {
-		t.Errorf("exit code %d:\n%s", code, out)
+		if out, code := w.run(t.Context(), "test-alert", "--wait", "2s"); code != 1 || !strings.Contains(out, want) {
+			t.Errorf("exit code %d, want %q:\n%s", code, want, out)
+		}
 	}
 }
