@@ -184,6 +184,9 @@ func (a *app) sayUnderstood(in intent.Intent, set *playbooks.Set) {
 
 var terminalVerbs = []intent.Verb{intent.Diagnose, intent.Changes, intent.Postmortem, intent.Lookup, intent.Owner, intent.Explanation}
 
+// otherCommands answer the questions that the bot offers, but that diagnose doesn't take.
+var otherCommands = map[intent.Verb]string{intent.List: "kafka-oncall incident list", intent.Help: "kafka-oncall --help"}
+
 // checkIntent refuses words that don't lead to one diagnosis: a script must not get another's exit code.
 func checkIntent(in intent.Intent, known intent.Known) error {
 	switch {
@@ -198,7 +201,11 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 	case in.Unknown != "", in.Doubted:
 		var nearest []string
 		for _, offer := range in.ListOffers() {
-			nearest = append(nearest, offer.Caption())
+			caption := offer.Caption()
+			if command := otherCommands[offer.Verb]; command != "" {
+				caption += " (" + command + ")"
+			}
+			nearest = append(nearest, caption)
 		}
 		return usage("%s I can answer these:\n  %s", in.NotUnderstood(), strings.Join(nearest, "\n  "))
 	}
