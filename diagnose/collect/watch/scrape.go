@@ -62,7 +62,7 @@ func newBasicsMetrics(w *Watcher) *basicsMetrics {
 		cacheSlots:      desc("fetch_session_slots", "Size of a broker's fetch session cache: max.incremental.fetch.session.cache.slots. It needs DescribeConfigs on the cluster.", "broker"),
 		cacheDemand:     desc("fetch_session_demand", "Group members and replica fetchers that read from a broker, without those known to use no fetch session. Consumers outside groups are not counted.", "broker"),
 		unread:          desc("group_unread_records", "Lag of a group without members. Only groups that consumed within a day, the 100 largest.", "group"),
-		unhealthy:       desc("group_unwell", "1 for a group that is unwell by its lag, with its worst sign. The 100 most urgent.", "group", "sign", "urgency"),
+		unhealthy:       desc("group_unwell", "1 for a group that is unhealthy by its lag, with its worst sign. The 100 most urgent.", "group", "sign", "urgency"),
 		timeLag:         desc("group_lag_seconds", "Age of the oldest record that a group has not committed, estimated from samples of end offsets. Absent while it is unknown. The 2,000 largest.", "group"),
 		still:           desc("group_still_seconds", "For how long the slowest partition of a group with members has had lag and not moved. Only from two lag samples on, the 100 longest.", "group"),
 	}
