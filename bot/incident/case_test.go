@@ -148,6 +148,18 @@ func TestThePastOfAnEvictionStays(t *testing.T) {
 	}
 }
 
+func TestALoopGetsItsTriggerWhileTheGroupIsEmpty(t *testing.T) {
+	r := newRig(t)
+	loop := evicted(diagnose.Undecided, r.now, 7, time.Minute)
+	loop.urgency, loop.sign = diagnose.ActNow, diagnose.SignStalled
+	r.begin(orders, loop)
+
+	loop.class = diagnose.PollInterval
+	r.set(orders, empty, loop)
+	r.run(time.Minute)
+	r.wantCause(orders, diagnose.PollInterval, diagnose.ActNow)
+}
+
 func TestACauseReturnsOnlyWithAFurtherEviction(t *testing.T) {
 	r := newRig(t)
 	first := evicted(diagnose.PollInterval, r.now, 1, 5*time.Minute)

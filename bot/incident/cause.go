@@ -28,7 +28,9 @@ func (c *Case) followCause(r *Reading, diagnosis *diagnose.Diagnosis, now time.T
 	isOtherCause := c.Subject.IsGroup() && namesCause(cause) && !causeOf(cause).includes(causeOf(finding))
 	beginsOutage := r.level() >= Outage && episode.Level < Outage // its mention must name the right cause
 
-	switch {
+	switch explanation := c.findExplanationIn(diagnosis); {
+	case explanation > 0:
+		c.name(new(withFirst(*diagnosis, explanation)), now)
 	case c.followsAnswer(finding, r), c.isSymptomOf(finding, r):
 		c.name(diagnosis, now)
 	case c.knowsLess(finding):
@@ -150,6 +152,20 @@ func (c *Case) findCauseIn(diagnosis *diagnose.Diagnosis) int {
 	return slices.IndexFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
 		isSameCause := causeOf(cause).includes(causeOf(finding)) && finding.Subject == cause.Subject
 		return isSameCause && (tellSameLoss(cause, finding) || cause.Class.Is(diagnose.KillsMembers))
+	})
+}
+
+// findExplanationIn returns the index of a finding that names the trigger of the card's unexplained eviction, or -1. It
+// counts only behind a symptom, such as the group being empty between two rounds of a loop.
+func (c *Case) findExplanationIn(diagnosis *diagnose.Diagnosis) int {
+	cause := c.Cause()
+	if !eviction.IsUnexplained(cause) || !diagnosis.Primary().Class.Is(diagnose.Symptom) {
+		return -1
+	}
+
+	return slices.IndexFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
+		isSameLoss := eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))
+		return finding.Family == diagnose.FamilyEvictionTrigger && finding.Subject == cause.Subject && isSameLoss
 	})
 }
 

@@ -178,6 +178,11 @@ func (k kafka) diagnoseGroup(result *Result, isLeaderless bool) {
 	}
 	diagnosis.Health = []diagnose.Health{health}
 	diagnosis.Findings = append(diagnosis.Findings, t.describe(subject))
+	for i, further := range k.troubles[subject] {
+		if i > 0 {
+			diagnosis.Findings = append(diagnosis.Findings, further.describe(subject))
+		}
+	}
 	if t.evictions != (diagnose.Evictions{}) {
 		t.evictions.Group = subject.Name
 		diagnosis.Evictions = []diagnose.Evictions{t.evictions}
