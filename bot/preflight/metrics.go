@@ -108,9 +108,14 @@ func (f *findings) reportPartialAnswer(ctx context.Context, site Site, e diagnos
 	for _, signal := range diagnose.BrokerSignals() {
 		for _, broker := range e.Brokers {
 			metric := broker.Signals[signal]
-			isPartial = isPartial || metric.Status == diagnose.StatusPartial
 
-			if _, isNeeded := needed[signal]; isNeeded && metric.Status == diagnose.StatusPartial && len(metric.Series) == 0 {
+			// A stale metric is partial because its exporter has stopped, which is reported for that broker.
+			if metric.Status != diagnose.StatusPartial || metric.Stale {
+				continue
+			}
+
+			isPartial = true
+			if _, isNeeded := needed[signal]; isNeeded && len(metric.Series) == 0 {
 				missing = appendOnce(missing, cmp.Or(signal.MBean().Name, signal.MBean().Attribute, string(signal)))
 			}
 		}

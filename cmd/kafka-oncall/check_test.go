@@ -153,10 +153,16 @@ func (w *world) startKafka() string {
 	return c.ListenAddrs()[0]
 }
 
-// monitoring is a Prometheus with an hour of samples until now.
+// monitoring is a Prometheus whose samples begin 20 minutes ago. They reach into the future, so that they don't go
+// stale during a slow test.
 func (w *world) monitoring() http.Handler {
 	w.t.Helper()
 	st, now := promstore.New(), time.Now()
+	end := now.Add(time.Hour)
+	if w.silent > 0 {
+		end = now.Add(-w.silent)
+	}
+
 	var text strings.Builder
 	for _, line := range strings.Split(worldSeries, "\n") {
 		series, value, _ := strings.Cut(line, " ")
@@ -168,11 +174,13 @@ func (w *world) monitoring() http.Handler {
 		if w.drop != "" && regexp.MustCompile(w.drop).MatchString(series) {
 			continue
 		}
-		for at := now.Add(-20 * time.Minute); at.Before(now.Add(-w.silent)); at = at.Add(15 * time.Second) {
+		for at := now.Add(-20 * time.Minute); at.Before(end); at = at.Add(15 * time.Second) {
 			fmt.Fprintf(&text, "%s{cluster=\"prod\",instance=\"b0:7071\",broker_id=\"0\"%s} %s %d\n", name, rest, value, at.UnixMilli())
 		}
 	}
-	fmt.Fprintf(&text, "up{job=\"kafka-oncall\",instance=\"bot:8080\"} 1 %d\n", now.Add(-time.Second).UnixMilli())
+	for at := now.Add(-time.Second); at.Before(now.Add(time.Hour)); at = at.Add(time.Minute) {
+		fmt.Fprintf(&text, "up{job=\"kafka-oncall\",instance=\"bot:8080\"} 1 %d\n", at.UnixMilli())
+	}
 	if _, err := st.Load(strings.NewReader(text.String())); err != nil {
 		w.t.Fatal(err)
 	}

@@ -76,6 +76,7 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 		{"no rule has series", func(w *world) { w.rules = strings.ReplaceAll(worldRules, "kafka_", "other_") }, 0, "no alert rule that has series of prod", "✓ Alert"},
 		{"one rule has no series", func(w *world) { w.drop = "kafka_group_lag" }, 0, "not checked, as I found no series: KafkaLag", "2 alerts"},
 		{"metrics have ended", func(w *world) { w.silent = 3 * time.Minute }, 1, "no metrics of broker 0 any more", "✓ Metrics"},
+		{"ended metrics are no partial answer", func(w *world) { w.silent = 3 * time.Minute }, 1, "Fix its exporter", "Thanos"},
 		{"no broker is listed", func(w *world) { w.metadata = func(*kmsg.MetadataResponse) {} }, 1, "✗ Brokers of prod", "✓ Brokers"},
 		{"ACLs can't be listed", func(w *world) { w.without("Describe cluster") }, 1, "allow.everyone.if.no.acl.found=true", "every permission"},
 		{"Connect is away", func(w *world) { w.more = `    connect: {url: "http://CLOSED"}` }, 0, "Check the port in clusters[0].connect.url", "✓ Connect"},
