@@ -11,8 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
@@ -125,6 +127,19 @@ func TestArgumentsWithoutACluster(t *testing.T) {
 		code := run(t.Context(), append([]string{"diagnose"}, c.args...), strings.NewReader(""), &out, &out, nil)
 		if code != c.code || !strings.Contains(out.String(), c.want) {
 			t.Errorf("%q: exit code %d:\n%s", c.args, code, &out)
+		}
+	}
+}
+
+func TestAnOfferThatDiagnoseDoesNotTakeNamesItsCommand(t *testing.T) {
+	t.Parallel()
+	in := intent.Intent{Doubted: true}
+	in.Nearest = []question.Question{{Kind: question.Incidents}, {Kind: question.Help}}
+
+	got := fmt.Sprint(checkIntent(in, intent.Known{}))
+	for _, want := range []string{"Which incidents are open? (kafka-oncall incident list)", "What can I ask? (kafka-oncall --help)"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %q", got, want)
 		}
 	}
 }
