@@ -156,15 +156,16 @@ func (c *Case) findCauseIn(diagnosis *diagnose.Diagnosis) int {
 }
 
 // findExplanationIn returns the index of a finding that names the trigger of the card's unexplained eviction, or -1. It
-// counts only behind a symptom, such as the group being empty between two rounds of a loop.
+// looks only if the leading finding is a symptom, as when the group is empty between two evictions of a loop.
 func (c *Case) findExplanationIn(diagnosis *diagnose.Diagnosis) int {
 	cause := c.Cause()
 	if !eviction.IsUnexplained(cause) || !diagnosis.Primary().Class.Is(diagnose.Symptom) {
 		return -1
 	}
 
+	shown := eviction.Describe(cause)
 	return slices.IndexFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
-		isSameLoss := eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))
+		isSameLoss := eviction.IsSameLoss(shown, eviction.Describe(finding))
 		return finding.Family == diagnose.FamilyEvictionTrigger && finding.Subject == cause.Subject && isSameLoss
 	})
 }

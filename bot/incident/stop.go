@@ -77,7 +77,7 @@ func (s *Stop) follow(r *Reading) {
 	// or a restart would hide a blocked partition.
 	awaitsTurn := r.Sign.QueuedCount > 0 && r.At.Sub(s.Seen) >= timeline.MinStallTimeout
 
-	// A rebalance only puts off the verdict on a partition that still gets no commits.
+	// While members come or go, a diagnosis reports no stall, even of a partition that still gets no commits.
 	mayHideStall := r.Sign.Kind == diagnose.SignUnsettled && len(r.Traits.Resting) > 0
 
 	if (hasProgressed || awaitsTurn) && !r.mayHaveStopped() && !mayHideStall {

@@ -23,7 +23,7 @@ the alert are listed first.
 
 The thread says that it is only a test. The bot mentions nobody for it, and it ends with
 this command. The configuration must name Alertmanager (alertmanager.url), and the bot
-must run. It posts at most five tests in ten minutes.
+must run. The bot posts at most five tests in ten minutes.
 
 Exit code 0 when the thread is there, 1 when it is not.`,
 		Example: "  kafka-oncall test-alert --config config.yaml",

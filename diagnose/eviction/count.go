@@ -58,12 +58,12 @@ func (d Departures) ListLatestEvictions() Departures {
 	return evictions
 }
 
-// FindQuietNeeded returns how long a loop must go without an eviction to be over: it has to miss its turn twice.
+// FindQuietNeeded returns how long a loop must go without an eviction to be over: two must have been due.
 func FindQuietNeeded(longestPause time.Duration) time.Duration { return min(2*longestPause, time.Hour) }
 
-// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows, which is at least five
-// minutes after the last one. It is zero without a loop, and once a restart has followed. So only news can move it: an
-// eviction, or a restart.
+// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows. That time is at least
+// five minutes after the last eviction, and only an eviction or a restart moves it. The result is zero without a loop,
+// and once a restart has followed.
 func (d Departures) FindLoopEnd() time.Time {
 	const shortestWatch = 5 * time.Minute
 

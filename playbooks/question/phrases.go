@@ -306,9 +306,9 @@ var (
 	atOnce = compile("at once|same time|together|simultaneously|in parallel")
 	// imagines turns a lookup into a question about what isn't so yet.
 	imagines = compile("if|would|will|going to")
-	// asksLeave begins a question about doing something, unless that is only to look.
-	asksLeave = compile("^(can|could|may|should|shall) WE")
-	onlyLooks = compile("WE (see|get|have|list|check|know|find|view|look)")
+	// asksPermission begins a question about doing something. With onlyLooks, that something changes nothing.
+	asksPermission = compile("^(can|could|may|should|shall) WE")
+	onlyLooks      = compile("WE (see|get|have|list|check|know|find|view|look)")
 	// adverbs may stand anywhere in a lookup.
 	adverbs = compile("right now|now|currently|at the moment|at present|please|exactly|actually|still|today|in total")
 	names   = compile("named_group|named_topic|named_broker")

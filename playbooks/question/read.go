@@ -109,15 +109,16 @@ func dropListedHolders(words []Word) (kept []Word) {
 		followsHolder := last > 0 && isHolder(kept[last]) && !kept[last].Asks && slices.Contains([]string{"which", "what"}, kept[last-1].Text)
 		joinsHolder := (words[i].Text == "or" || words[i].Text == "and") && i+1 < len(words) && isHolder(words[i+1])
 
-		switch {
-		case followsHolder && joinsHolder:
-			i++
-			kept[last].Ends, kept[last].Asks = words[i].Ends, words[i].Asks
-		case followsHolder && kept[last].Ends && isHolder(words[i]):
-			kept[last].Ends, kept[last].Asks = words[i].Ends, words[i].Asks
-		default:
+		continuesList := followsHolder && (joinsHolder || (kept[last].Ends && isHolder(words[i])))
+		if !continuesList {
 			kept = append(kept, words[i])
+			continue
 		}
+
+		if joinsHolder {
+			i++
+		}
+		kept[last].Ends, kept[last].Asks = words[i].Ends, words[i].Asks
 	}
 
 	return kept
@@ -215,7 +216,7 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	reportsSymptom := !c.InThread && !c.isAsked() && isVague && (c.hasSymptom() || denies.matches(c.text) || c.addClasses(Question{}).Cause != "")
 
 	isUnanswerable := slices.ContainsFunc(found, func(q Question) bool { return q.Kind == Unknown })
-	isImagined := len(found) > 0 && c.asksBeyond(found[len(found)-1].Kind)
+	isImagined := len(found) > 0 && c.imaginesChange(found[len(found)-1].Kind)
 
 	switch {
 	case reportsSymptom:
@@ -229,10 +230,10 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	return Reading{Sure: found}, isVague
 }
 
-// asksBeyond reports whether a clause has the words of a lookup, but asks about what isn't so yet. Only the answer about
-// protocols goes into a change.
-func (c clause) asksBeyond(kind Kind) bool {
-	proposesChange := asksLeave.matches(c.text) && !onlyLooks.matches(c.text) && kind != Protocol
+// imaginesChange reports whether a clause has the words of a lookup, but asks about what isn't so yet. "Can we move to
+// the new protocol?" stays a lookup, because the answer on protocols names the command that checks such a move.
+func (c clause) imaginesChange(kind Kind) bool {
+	proposesChange := asksPermission.matches(c.text) && !onlyLooks.matches(c.text) && kind != Protocol
 	return kind.IsLookup() && (imagines.matches(c.text) || proposesChange)
 }
 

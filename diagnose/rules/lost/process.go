@@ -276,7 +276,8 @@ func lostHeartbeatsBeforeDrop(ages []age, f *Features) bool {
 	return !f.Static && f.AtSession != TooLong && slices.ContainsFunc(ages, isStale)
 }
 
-// findOverdueHeartbeat returns the age from which a heartbeat is unusually old for a client, whose interval is unknown.
+// findOverdueHeartbeat returns the age from which a client's last heartbeat is unusually old, and 0 without scrapes. No
+// metric has heartbeat.interval.ms, but the median age is about half of that interval.
 func findOverdueHeartbeat(ages []age) time.Duration {
 	if len(ages) == 0 {
 		return 0
